@@ -40,7 +40,7 @@ add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 # Not optimised: that halves the build, and the unit tests take a minute longer only.
 set(CMAKE_CXX_FLAGS_SANITIZE "-O0 -g1 -fno-omit-frame-pointer")
 
-# For the demo, and for what is only compiled to see that it compiles.
+# For the demo, daily work and `make test`, and for what is only compiled to see that it compiles.
 set(CMAKE_CXX_FLAGS_QUICK "-O0 -g0")
 
 find_program(CCACHE ccache)

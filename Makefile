@@ -1,15 +1,17 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
+FOR_DEMO := scripts/packages scripts/packages.demo
 FOR_TESTS := scripts/packages.product scripts/packages.test
 .PHONY: client install package prompts reference screenshots pictures help setup dev build asan demo test check lint bench live soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install what the build lacks
 	@scripts/setup
-dev:           ## As build, without looking for missing packages
-	@scripts/build release ez
-build: setup   ## The optimised ez: build/bin/ez
+dev:           ## ez for daily work, not optimised: build/bin/ez
+	@scripts/setup $(FOR_DEMO)
+	@scripts/build quick ez
+build: setup   ## The optimised ez, for a server: build/bin/ez
 	@scripts/build release ez
 install: setup ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
 	@scripts/build package ez
@@ -31,22 +33,22 @@ asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
 demo:          ## Build, and show a review, two jobs, a change to many files and a product; needs no key
 	@scripts/demo
-test: setup    ## Build, and run every test but the long ones
-	@scripts/setup $(FOR_TESTS) scripts/packages.lint
+test:          ## Unit tests, the simulation and each feature's main path; EZ_SUITE=all adds what CI runs
+	@scripts/setup $(FOR_DEMO) $(if $(EZ_SUITE),$(FOR_TESTS) scripts/packages.lint,scripts/packages.product)
 	@scripts/test
-check: setup   ## Build, lint, and test what the uncommitted and unpushed changes concern
-	@scripts/setup $(FOR_TESTS) scripts/packages.lint
+check:         ## Build, lint, and test what the uncommitted and unpushed changes concern
+	@scripts/setup $(FOR_DEMO) $(FOR_TESTS) scripts/packages.lint
 	@scripts/test --changed
-screenshots: build ## Every page of the console as PNG, in build/screenshots
+screenshots: dev ## Every page of the console as PNG, in build/screenshots
 	@scripts/setup $(FOR_TESTS)
-	@EZ_BINARY=build/release/bin/ez scripts/python tests/console/screenshots.py build/screenshots
-pictures: build ## Draw the README's pictures from the demo and a replayed product
+	@scripts/python tests/console/screenshots.py build/screenshots
+pictures: dev  ## Draw the README's pictures from the demo and a replayed product
 	@scripts/setup $(FOR_TESTS)
 	@scripts/demo < /dev/null
-	@EZ_BINARY=$(CURDIR)/build/release/bin/ez scripts/python tests/console/pictures.py
-reference: build ## Make the parts of the manual that come from the product anew
+	@scripts/python tests/console/pictures.py
+reference: dev ## Make the parts of the manual that come from the product anew
 	@scripts/reference
-prompts: build ## Write the snapshots of what agents are told anew
+prompts: dev   ## Write the snapshots of what agents are told anew
 	@cd tests/e2e && EZ_UPDATE_PROMPTS=1 ../../scripts/python -m unittest test_asked_changes.AskedTest test_auctions test_do_follow_up test_env_setup.WordingTest test_final_check \
 	  test_apply.Applying test_goal_access test_goal_design test_goal_disputes test_goal_exploration test_goal_jobs test_goal_launch test_goal_test_files test_goal_scale test_goal_starters.OwnStarterTest test_goal_starters.FindingsTest test_goal_starters.NotesTest test_goal_sync.BesideTest test_new test_overlaps test_prompts test_review_findings.ReviewerTest test_sessions \
 	  test_stops.GoingOn test_stops.Reviews
@@ -65,7 +67,7 @@ else
 	@scripts/python bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \
 	  $(if $(SHOP),--shop "$(SHOP)") $(if $(AGENT),--agent "$(AGENT)") $(if $(PYTHON),--python "$(PYTHON)") $(if $(PROBLEMS),--problems $(PROBLEMS))
 endif
-soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, SMALL=1 for the smallest sizes
+soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, PARTS=--oldest for half an hour, SMALL=1 for the smallest sizes
 	@scripts/soak $(PARTS)
 mutate: setup  ## Plant bugs and see that the simulation finds each; about half an hour
 	@scripts/mutate

@@ -22,7 +22,7 @@ endfunction()
 
 # Sets `out` to what a target compiles instead of its sources: files that include several of them each (the groups of
 # cmake/unity_groups.py), so that headers are read and templates instantiated once. A name that is defined twice in a
-# group, although it was not when the build was configured, is reported by the compiler: `cmake build/release` groups
+# group, although it was not when the build was configured, is reported by the compiler: `cmake build/quick` groups
 # anew. EZ_UNITY=OFF compiles every source alone, as scripts/mutate's builds do.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(ez_unity out target)
@@ -117,7 +117,7 @@ function(ez_module name)
     ez_level(${name}_tests test)
     ez_add_test(${name}_tests)
     add_dependencies(unit_tests ${name}_tests)
-    set_tests_properties(${name}_tests PROPERTIES LABELS unit)  # scripts/test runs these under the sanitizers
+    set_tests_properties(${name}_tests PROPERTIES LABELS unit)  # CI runs these under the sanitizers
   endif()
 endfunction()
 

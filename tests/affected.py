@@ -4,17 +4,20 @@ import subprocess
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+import suites
+
 TESTS = Path(__file__).resolve().parent
-ALWAYS = {"lint", "tidy_reference"}
+ALWAYS = {"lint", "tidy_growth", "tidy_reference"}
+UNLISTED = ["units", *suites.FIRST]  # what `make test` runs
 RULES = [line.split() for line in (TESTS / "affected.txt").read_text(encoding="utf-8").splitlines() if line and line[0] != "#"]
 
 
 def changed_files(root: Path) -> list[str]:
-    """Since the commit from which scripts/lint starts."""
-    def git(*arguments: str, check: bool = True) -> str:
-        return subprocess.run(["git", "-C", root, *arguments], capture_output=True, text=True, check=check).stdout
+    """Since scripts/base-commit."""
+    def git(*arguments: str) -> str:
+        return subprocess.check_output(["git", "-C", root, *arguments], text=True)
 
-    base = git("merge-base", "HEAD", "origin/main", check=False) or git("merge-base", "HEAD", "main", check=False) or "HEAD"
+    base = subprocess.check_output([root / "scripts/base-commit"], text=True)
     names = git("diff", "--name-only", "--no-renames", "-z", base.strip()) + git("ls-files", "--others", "--exclude-standard", "-z")
     return sorted(filter(None, names.split("\0")))
 
@@ -32,7 +35,7 @@ def users_of(file: Path) -> set[Path]:
 
 
 def by_table(path: str) -> set[str]:
-    names = next((rule[1:] for rule in RULES if fnmatchcase(path, rule[0])), ["*"])
+    names = next((rule[1:] for rule in RULES if fnmatchcase(path, rule[0])), UNLISTED)
     return {f"e2e_tests{name}" if name.startswith(".") else name for name in names}
 
 

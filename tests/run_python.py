@@ -2,7 +2,9 @@
 """Runs the unittest files of one folder, as far as soak.txt lets it, and leaves a report that scripts/test adds up.
 
 usage: scripts/python tests/run_python.py FOLDER PATTERN REPORT.xml
+PATTERN is that of the files, or @GROUP for a group of main.txt. EZ_WITHOUT_MAIN=1 leaves the main tests out of the files.
 """
+import os
 import sys
 import time
 import unittest
@@ -11,6 +13,7 @@ from pathlib import Path
 from typing import Iterator
 
 import soak_list
+import suites
 
 MAX_TEXT = 4000  # characters of a failure that the report keeps: its end, where the assertion is
 
@@ -65,12 +68,17 @@ def main() -> int:
     sys.path.insert(0, folder)
     # Each program would compile the same helpers again. The tree stays free of bytecode.
     sys.pycache_prefix, sys.dont_write_bytecode = str(Path(__file__).resolve().parents[1] / "build/bytecode"), False
+    if pattern.startswith("@"):
+        found, elsewhere = unittest.defaultTestLoader.loadTestsFromNames(suites.main_tests(pattern[1:])), []
+    else:
+        found = unittest.defaultTestLoader.discover(folder, pattern=pattern, top_level_dir=folder)
+        elsewhere = suites.main_tests() if os.environ.get("EZ_WITHOUT_MAIN") else []
     names = []
     chosen = unittest.TestSuite()
-    for test in flatten(unittest.defaultTestLoader.discover(folder, pattern=pattern, top_level_dir=folder)):
+    for test in flatten(found):
         names.append(test.id())
         # The loader makes a test of its own for a file that cannot be imported.
-        if soak_list.runs(test.id()) or test.id().startswith("unittest."):
+        if (soak_list.runs(test.id()) and test.id() not in elsewhere) or test.id().startswith("unittest."):
             chosen.addTest(test)
     result = unittest.TextTestRunner(verbosity=2, stream=sys.stdout, resultclass=TimedResult).run(chosen)
     Path(report).parent.mkdir(parents=True, exist_ok=True)

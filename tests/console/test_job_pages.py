@@ -5,10 +5,10 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from tools import node_packages
 from world import chromium
 
-from harness import EZ, Server  # isort: skip  (world puts its folder on the path)
+import browser_tools  # isort: skip  (world puts its folder on the path)
+from harness import EZ, Server  # isort: skip
 from scripted_agents import answers  # isort: skip
 from test_do import DoCase  # isort: skip
 
@@ -29,9 +29,7 @@ PASSWORD = "four plain words here"
 
 class Jobs(DoCase):
     def test_jobs_are_started_steered_and_applied(self) -> None:
-        packages = node_packages()  # skips early
-        if chromium() is None:
-            self.skipTest("Chromium is not installed")
+        packages = Path(browser_tools.shown().partition(",")[0]).parent  # the demo's, which have Playwright and axe too
         self.commit({"pay/card.py": "FEE = round(price * 3, 2)\n", "mean.py": "def mean(xs): return sum(xs) / len(xs) if xs else 0\n"})
         types = {name: {"runner": "cli", "models": [name], "limits": {"checks": 0}, "cli": {"events": "text", "command": ["bash", "-ec", script, "{prompt_file}"]}}
                  for name, script in (("author", AUTHOR), ("other", REVIEWER))}

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Self
 
 ROOT = Path(os.environ.get("EZ_SOURCE_DIR", Path(__file__).resolve().parents[2]))
-EZ = str(Path(os.environ.get("EZ_BINARY", ROOT / "build/release/bin/ez")).resolve())
+EZ = str(Path(os.environ.get("EZ_BINARY", ROOT / "build/bin/ez")).resolve())
 sys.path.append(str(Path(__file__).resolve().parents[1] / "provider"))  # for strict_provider
 PATIENCE = 60.0
 SOAK = bool(os.environ.get("EZ_SOAK"))  # for tests that do more in a part of `make soak` (tests/soak.txt)

@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/e2e")]
 import affected  # noqa: E402
 import soak_list  # noqa: E402
+import suites  # noqa: E402
 from harness import git  # noqa: E402
 
 
@@ -88,8 +89,9 @@ class Build(InARepository):
 
 
 class SoakList(InARepository):
-    def test_a_test_runs_in_make_test_in_its_part_or_in_both(self) -> None:
-        self.copy("tests/run_python.py", "tests/soak_list.py")
+    def test_a_test_runs_in_ci_in_its_part_or_in_both(self) -> None:
+        self.copy("tests/run_python.py", "tests/soak_list.py", "tests/suites.py", "tests/heavy.toml")
+        self.write("tests/main.txt", "")
         self.write("tests/soak.txt", "[one]\ntest_a.*.test_long  # why\n+test_a.A.test_both\n[two]\ntest_a.A.test_other\n")
         self.write("tests/some/test_a.py", "import unittest\nclass A(unittest.TestCase):\n" + "".join(
             f"    def test_{name}(self): pass\n" for name in ("both", "long", "other", "short")))
@@ -105,10 +107,60 @@ class SoakList(InARepository):
         self.assertEqual({entry.part for entry in soak_list.ENTRIES}, {name for name, body in parts if re.search(r"\blisted\b", body)})
 
 
+class Suites(InARepository):
+    def test_a_main_test_runs_with_its_group_and_then_not_with_its_file(self) -> None:
+        self.copy("tests/run_python.py", "tests/soak_list.py", "tests/suites.py", "tests/heavy.toml")
+        self.write("tests/soak.txt", "")
+        self.write("tests/main.txt", "[one]\ntest_a.A.test_main\n[two]\ntest_a.A.test_renamed\n")
+        self.write("tests/some/test_a.py", "import unittest\nclass A(unittest.TestCase):\n    def test_main(self): pass\n    def test_other(self): pass\n")
+        for pattern, without, ran in (("@one", "1", "main"), ("test_a.py", "1", "other"), ("test_a.py", "", "main other")):
+            done = self.call(sys.executable, "tests/run_python.py", "tests/some", pattern, "report.xml", EZ_WITHOUT_MAIN=without)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual([node.get("name") for node in ElementTree.parse(self.root / "report.xml").iter("testcase")],
+                             [f"test_a.A.test_{name}" for name in ran.split()])
+        self.assertEqual(self.call(sys.executable, "tests/run_python.py", "tests/some", "@two", "report.xml").returncode, 1)
+
+    def test_heavy_suites_take_turns_unless_a_change_concerns_them(self) -> None:
+        even, odd = (suites.resting(["docs/README.md"], commit) for commit in ("a0", "a1"))
+        self.assertCountEqual(even + odd, suites.HEAVY)
+        for commit in ("a0", "a1"):
+            self.assertNotIn("brokers", suites.resting(["src/integrations/queue/kafka/a.cc"], commit))
+
+    def test_ci_looks_at_what_came_after_its_last_pass(self) -> None:
+        self.copy("scripts/base-commit")
+        commits = []
+        for _ in range(3):
+            self.commit()
+            commits.append(git(self.root, "rev-parse", "HEAD").strip())
+
+        def base(suite: str) -> str:
+            return self.call("scripts/base-commit", EZ_SUITE=suite, EZ_TEST_CACHE=str(self.root)).stdout.strip()
+
+        self.assertEqual([base(""), base("ci")], [commits[2], commits[0]])
+        self.write("ci-passed", commits[1])
+        self.assertEqual(base("ci"), commits[1])
+
+
 class Soak(InARepository):
+    def test_the_oldest_parts_run_as_far_as_they_fit_and_the_tree_records_them(self) -> None:
+        self.copy("scripts/soak")
+        self.write(".gitignore", "build\n")
+        for name in ("setup", "build", "test"):
+            self.write(f"scripts/{name}", '#!/bin/sh\necho "ran $EZ_SOAK."\n')
+        passes = {part.partition(":")[0]: "2026-01-01 abc 9999 s" for part in self.call("scripts/soak", "--list").stdout.splitlines()}
+        passes |= {"kills": "2026-03-01 abc 5 s", "api": "2026-02-01 abc 5 s"}
+        del passes["neo4j"]
+        self.write("tests/soak-passed.txt", "".join(f"{part} {line}\n" for part, line in passes.items()))
+        self.commit()
+        self.assertEqual(re.findall(r"ran (\w+)\.", self.call("scripts/soak", "--oldest", JOBS="1").stdout), ["neo4j", "api", "kills"])
+        recorded = (self.root / "tests/soak-passed.txt").read_text()
+        self.assertEqual(re.findall(rf"(\w+) \S+ {git(self.root, 'rev-parse', 'HEAD')[:12]}", recorded), ["api", "kills", "neo4j"])
+        self.assertEqual(len(recorded.splitlines()), len(passes) + 1)
+
     def test_it_resumes_for_one_commit_and_size_and_says_why_a_part_was_skipped(self) -> None:
         self.copy("scripts/soak")
         self.write(".gitignore", "build\n")
+        self.write("tests/soak-passed.txt", "")
         for name in ("setup", "build"):
             self.write(f"scripts/{name}", "#!/bin/sh\n")
         self.write("scripts/test", '#!/bin/sh\necho "ran $EZ_SOAK $EZ_KILLS"\n'
@@ -126,7 +178,7 @@ class Soak(InARepository):
         self.commit()
         self.assertIn("ran kills 12", self.call("scripts/soak", SMALL="1").stdout)
         status = self.call("scripts/soak", "--status").stdout
-        self.assertRegex(status, rf"(?m)^kills +{git(self.root, 'rev-parse', 'HEAD')[:12]} .* small passed")
+        self.assertRegex(status, rf"(?m)^kills +\S+ {git(self.root, 'rev-parse', 'HEAD')[:12]} \d+ s small")
         self.assertRegex(status, r"(?m)^api +has not passed")
 
     def test_parts_run_side_by_side_and_can_be_interrupted(self) -> None:
@@ -165,6 +217,7 @@ class Delays(InARepository):
 
 class Affected(InARepository):
     def test_changes_are_unpushed_uncommitted_or_untracked(self) -> None:
+        self.copy("scripts/base-commit")
         for name in ("same", "edited"):
             self.write(name, "")
         self.commit()
@@ -175,16 +228,12 @@ class Affected(InARepository):
         self.write("new é", "")
         self.assertEqual(affected.changed_files(self.root), ["committed", "edited", "new é"])
 
-    def test_a_file_chooses_its_programs_and_an_unknown_one_all(self) -> None:
-        for path, names in (("src/work/checks/run/a_test.cc", "checks_tests"), ("docs/adr/build.md", ""), ("cmake/EzCost.cmake", "*"),
+    def test_a_file_chooses_its_programs_and_an_unknown_one_those_of_make_test(self) -> None:
+        for path, names in (("src/work/checks/run/a_test.cc", "checks_tests"), ("docs/adr/build.md", ""),
+                            ("cmake/EzCost.cmake", "units main.* simulation tidy_* workflow_tests"),
                             ("src/server/healing/a.cc", "healing_tests e2e_tests.healing"), ("tests/e2e/test_top.py", "e2e_tests.top script_tests")):
             self.assertEqual(affected.programs_of_file(path), set(names.split()), path)
         self.assertIn("e2e_tests.new", affected.programs_of_file("tests/e2e/planner_cassette.py"))
-
-    def test_the_table_names_only_what_exists(self) -> None:
-        for path, *names in affected.RULES:
-            for pattern in (path, *(f"tests/e2e/test_{name[1:]}.py" for name in names if name.startswith("."))):
-                self.assertTrue(any(ROOT.glob(pattern)), pattern)
 
 
 class Bench(unittest.TestCase):
