@@ -49,9 +49,11 @@ if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
       CCACHE_PCH_EXTSUM=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
-find_program(MOLD mold)
-if(MOLD AND NOT APPLE)
-  set(CMAKE_LINKER_TYPE MOLD)
+# Debian 13's mold cannot read a linker script that GCC 16 adds, so it may serve Clang only.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=mold EZ_MOLD_LINKS)
+if(EZ_MOLD_LINKS AND NOT APPLE)
+  add_link_options($<$<LINK_LANGUAGE:CXX>:-fuse-ld=mold>)
 endif()
 
 # Builds on other machines must not depend on where the clone lives, and no machine path enters the binary.
