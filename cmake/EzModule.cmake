@@ -132,7 +132,7 @@ function(ez_add_test target)
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   set(limit 900)
   if(EZ_SANITIZE STREQUAL "thread")
-    set(limit 3600)  # the soak part `threads` also runs the long tests that `make test` leaves out
+    set(limit 3600)  # the soak part `threads` also runs the long tests that CI leaves out
   endif()
   # Frames stay on the stack, as with GCC: without optimisation nearly every call would allocate one.
   set_tests_properties(${target} PROPERTIES TIMEOUT ${limit} ENVIRONMENT

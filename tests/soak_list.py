@@ -1,4 +1,4 @@
-"""Reads soak.txt: which tests `make test` leaves for `make soak`. EZ_SOAK names the part that is running."""
+"""Reads soak.txt: which tests CI leaves for `make soak`. EZ_SOAK names the part that is running."""
 import os
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -10,7 +10,7 @@ PART = os.environ.get("EZ_SOAK", "")
 class Entry(NamedTuple):
     part: str
     pattern: str
-    stays: bool  # `make test` runs it too, at a smaller size
+    stays: bool  # CI runs it too, at a smaller size
 
 
 def parse(text: str) -> list[Entry]:
@@ -28,7 +28,7 @@ ENTRIES = parse(Path(__file__).with_name("soak.txt").read_text(encoding="utf-8")
 
 
 def patterns(part: str = PART) -> list[str]:
-    """Those of a part; without a part, those that `make test` leaves out."""
+    """Those of a part; without a part, those that CI leaves out."""
     return [entry.pattern for entry in ENTRIES if (entry.part == part if part else not entry.stays)]
 
 

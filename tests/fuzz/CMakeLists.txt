@@ -1,5 +1,5 @@
 # Fuzzers: <name>_fuzz.cc with its seeds in corpus/<name>/. scripts/fuzz builds and runs them.
-# Other builds can only compile them, which `make test` does, so that a changed interface is noticed.
+# Other builds can only compile them, which CI does, so that a changed interface is noticed.
 add_custom_target(fuzzer_objects)
 
 # ez_fuzzer(<name> [<module>...] [PARTS <glob>...] [LIBS <lib>...])
