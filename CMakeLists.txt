@@ -49,7 +49,8 @@ if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
       CCACHE_PCH_EXTSUM=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
-# Debian 13's mold cannot read a linker script that GCC 16 adds, so it may serve Clang only.
+# Debian 13's mold cannot read the linker scripts that GCC 16 adds, so it may serve Clang only. Our C needs none of them.
+list(FILTER CMAKE_C_IMPLICIT_LINK_LIBRARIES EXCLUDE REGEX "_asneeded$")
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=mold EZ_MOLD_LINKS)
 if(EZ_MOLD_LINKS AND NOT APPLE)
