@@ -55,7 +55,7 @@ class ReviewedChange(ExampleCase):
         shutil.copy(self.example / "agents.yaml", self.box.data)
         self.serve("author,reviewer")
         said = self.ez("do", "Totals are rounded twice; fix that", "--agent", "author", "--reviewer", "reviewer")
-        shown = (ROOT / "README.md").read_text().partition("    …\n")[2].partition("\n\n")[0]
+        shown = (ROOT / "README.md").read_text().partition("--agent author --reviewer reviewer\n    …\n")[2].partition("\n\n")[0]
         self.assertRegex(said, re.sub(r"[0-9a-f]{12}", "[0-9a-f]+", re.escape(textwrap.dedent(shown))) + "\n\n  ez review")
         self.assertIn("NaN", self.ez("review", "r1", "--plain"))
         self.assertIn("net += line.cents * (line.quantity ?? 1);", git(self.repository, "show", "ez/r1:invoice.js"))
